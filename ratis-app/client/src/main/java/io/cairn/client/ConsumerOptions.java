@@ -93,7 +93,10 @@ public final class ConsumerOptions {
         return with(copy -> copy.concurrency = calls);
     }
 
-    /** Returns a copy with which a new cursor begins at the given start. An existing cursor keeps its position. */
+    /**
+     * Returns a copy with which a new cursor begins at the given start. An existing cursor keeps its position. If records
+     * after the start were removed, the consumer stops with INVALID_REQUEST, unless it {@linkplain #skipRemoved skips} them.
+     */
     public ConsumerOptions startNewCursorAt(Start start) {
         return with(copy -> copy.start = Objects.requireNonNull(start, "start"));
     }

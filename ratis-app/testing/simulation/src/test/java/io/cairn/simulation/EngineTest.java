@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.JobSettlement;
+import io.cairn.api.log.ReadRequest;
 import io.cairn.client.DeadLetter;
 import io.cairn.client.NonRetryableException;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.NewRecord;
 import io.cairn.server.etcd.kv.KvWire;
+import io.cairn.store.logs.Trim;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Versions;
 import io.grpc.StatusRuntimeException;
@@ -27,7 +29,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The promises of consumers and workers that are not rows of the tables of errors. */
 class EngineTest {
@@ -102,6 +106,39 @@ class EngineTest {
                     trial.records(LogSelector.log("dead-letter/again")).getFirst(), ""));
             assertEquals(Wire.record(trial.records(LogSelector.log("in/1")).getLast(), ""), letter.record());
             assertTrue(letter.error().endsWith("second"), letter.error());
+        }
+    }
+
+    static Stream<Arguments> removedStarts() {
+        return Stream.of(Instance.Kind.values())
+                .flatMap(kind -> Stream.of(
+                                ReadRequest.newBuilder().setFrom(2),
+                                ReadRequest.newBuilder().setAfter(1),
+                                ReadRequest.newBuilder().setSinceMs(1))
+                        .map(start -> Arguments.of(kind, start.setLog("in/1").build())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("removedStarts")
+    void shouldCreateNoCursorAtARemovedStartUnlessItSkipsRemovedRecords(Instance.Kind kind, ReadRequest start) {
+        try (Trial trial = new Trial(kind, directory)) {
+            trial.run(1);
+            trial.append("a", "b", "c", "d");
+            trial.peer.apply(new Trim("in/1", 3));
+            trial.options.cursor =
+                    trial.options.cursor.toBuilder().setLog("in/1").build();
+            trial.options.start = start;
+
+            Instance strict = trial.start();
+            trial.run(15);
+            assertTrue(strict.engine.stopped().isCompletedExceptionally(), strict.engine.problems()::toString);
+            assertTrue(strict.engine.stopped().exceptionNow().getMessage().contains("choose a later start"));
+            assertEquals(List.of(), trial.peer.cursors());
+
+            trial.options.skipsRemoved = true;
+            Instance skipping = trial.start();
+            trial.run(5);
+            trial.assertDone(skipping, "c", "d");
         }
     }
 

@@ -32,6 +32,7 @@ final class Instance {
     static final class Options {
         CursorName cursor =
                 CursorName.newBuilder().setPrefix("in/").setName("c").build();
+        ReadRequest start = ReadRequest.getDefaultInstance();
         int shards = 1;
         int concurrency = 1;
         int batchSize = 1;
@@ -44,7 +45,7 @@ final class Instance {
         Settings settings() {
             return new Settings(
                     cursor,
-                    ReadRequest.getDefaultInstance(),
+                    start,
                     shards,
                     concurrency,
                     batchSize,

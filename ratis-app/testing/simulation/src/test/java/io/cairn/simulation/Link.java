@@ -125,7 +125,10 @@ final class Link implements Cluster {
     /** New cursors start at the oldest record. */
     @Override
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
-        return call(ReadResponse::getDefaultInstance);
+        // The model knows only cursors that begin before the first record of all.
+        return call(() -> request.getStartCase() == ReadRequest.StartCase.START_NOT_SET && !request.hasLog()
+                ? ReadResponse.getDefaultInstance()
+                : peer.read(view -> LogWire.read(view, request)));
     }
 
     @Override

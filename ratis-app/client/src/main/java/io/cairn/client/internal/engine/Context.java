@@ -4,9 +4,11 @@ import io.cairn.api.log.ClaimCursorRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.DescribeCursorResponse;
+import io.cairn.api.log.ReadRequest;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,9 +19,31 @@ record Context(Settings settings, Cluster cluster, EventLoop loop, Problems prob
         return settings.cursor();
     }
 
-    /** Returns the sequence number after which a new cursor begins. */
+    /**
+     * Returns the sequence number after which a new cursor begins. Fails with INVALID_REQUEST if records after the start
+     * were removed, unless the settings allow skipping them.
+     */
     CompletableFuture<Long> start() {
-        return cluster.read(settings.start().toBuilder().setLimit(1).build()).thenApply(Wire::beforeFirst);
+        return before(settings.start().toBuilder())
+                .exceptionallyCompose(
+                        failure -> Calls.cause(failure) instanceof CairnException gap && Failure.isGap(gap)
+                                ? startAfter(gap)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Long> startAfter(CairnException gap) {
+        if (!settings.skipsRemoved()) {
+            throw failure(
+                    Kind.INVALID_REQUEST,
+                    "cannot be created: " + gap.getMessage() + "; choose a later start, or skip removed records");
+        }
+        problems.skippedRemoved(gap);
+        ReadRequest.Builder start = settings.start().toBuilder();
+        return before(start.hasFrom() ? start.clearFrom() : start.setChecked(Long.MAX_VALUE));
+    }
+
+    private CompletableFuture<Long> before(ReadRequest.Builder start) {
+        return cluster.read(start.setLimit(1).build()).thenApply(Wire::beforeFirst);
     }
 
     /** Fails with INVALID_REQUEST if the cursor exists, and was created for other records or as another kind. */

@@ -14,10 +14,12 @@ import io.cairn.api.log.TakeJobsRequest;
 import io.cairn.api.log.TakeJobsResponse;
 import io.cairn.server.budget.MemorySpools;
 import io.cairn.server.budget.Spool;
+import io.cairn.server.rpc.LogErrors;
 import io.cairn.server.rpc.ResponseWriter;
 import io.cairn.store.View;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.logs.CursorWrite;
+import io.cairn.store.logs.GapException;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.logs.TakeJobs;
@@ -96,6 +98,15 @@ public final class LogWire {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    public static ReadResponse read(View view, ReadRequest request) {
+        LogReader reader = view.logs().reader(LogRequests.selector(request), request.getTag());
+        try {
+            return page(reader, reader.seek(LogRequests.start(request), () -> {}), (int) request.getLimit());
+        } catch (GapException e) {
+            throw LogErrors.of(e.gap());
         }
     }
 
