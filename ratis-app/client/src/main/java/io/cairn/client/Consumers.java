@@ -12,6 +12,7 @@ import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.PooledScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,7 +111,7 @@ final class Consumers {
         Map<String, String> context = tracing.current();
         List<RequestOp> wire = new ArrayList<>(operations.size());
         operations.forEach(operation -> wire.add((context.isEmpty() ? operation : operation.traced(context)).wire()));
-        return wire;
+        return Collections.unmodifiableList(wire);
     }
 
     private Thread newThread(String name, Runnable task) {

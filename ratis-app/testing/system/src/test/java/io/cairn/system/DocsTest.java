@@ -36,7 +36,7 @@ class DocsTest {
      */
     private static final Pattern FOREIGN = Pattern.compile(
             "io\\.cairn\\.shaded.*|Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
-                    + "|Error|OutOfMemoryError|TypeNotPresentException|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl|EventSource");
+                    + "|Error|OutOfMemoryError|TypeNotPresentException|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalArgumentException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl|EventSource");
 
     /** For all Markdown files, including code and tables, as {@code wc -w} counts. */
     private static final int WORDS_MAX = 75_000;
