@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -119,9 +120,9 @@ class ReplayTransaction extends ForwardingTransaction {
     public void cancel(Bytes id) {}
 
     private final class RecordedKeys implements MutableKeys {
-        private final TreeMap<String, @Nullable String> values;
+        private final NavigableMap<String, @Nullable String> values;
 
-        RecordedKeys(TreeMap<String, @Nullable String> values) {
+        RecordedKeys(NavigableMap<String, @Nullable String> values) {
             this.values = values;
         }
 

@@ -165,7 +165,7 @@ public final class CairnListeners implements SmartLifecycle {
         CompletableFuture<?>[] all =
                 consumers.stream().map(one -> one.consumer().stopped()).toArray(CompletableFuture[]::new);
         consumers.clear();
-        var unused = CompletableFuture.allOf(all).whenComplete((_, _) -> stopped.run());
+        CompletableFuture.allOf(all).whenComplete((_, _) -> stopped.run());
     }
 
     @Override

@@ -76,6 +76,7 @@ final class JobDispatch {
         turn.thenRun(() -> forget(queue, turn));
     }
 
+    @SuppressWarnings("UndefinedEquals") // A turn is found by its identity.
     private synchronized void forget(CursorId queue, CompletableFuture<Void> turn) {
         delayedTakes.computeIfPresent(queue, (_, turns) -> turns.remove(turn) && turns.isEmpty() ? null : turns);
     }

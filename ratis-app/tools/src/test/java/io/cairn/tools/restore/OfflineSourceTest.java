@@ -114,7 +114,7 @@ class OfflineSourceTest {
 
         Path largest = Collections.max(
                 DurableFiles.list(snapshot.resolve("files")),
-                Comparator.comparing(file -> file.toFile().length()));
+                Comparator.comparingLong(file -> file.toFile().length()));
         byte[] content = Files.readAllBytes(largest);
         content[content.length / 2] ^= 1;
         Files.write(largest, content);

@@ -4,6 +4,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.LogRecord;
 import io.cairn.client.internal.PageRecords;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** The records of a shard that have arrived and were not handled yet. */
@@ -61,7 +62,7 @@ final class RecordBuffer {
         while (batch.size() < countMax && (!isEmpty() || hasMore())) {
             batch.add(page.next());
         }
-        return batch;
+        return Collections.unmodifiableList(batch);
     }
 
     private boolean hasMore() {
