@@ -39,6 +39,8 @@ public final class RowCache {
 
     /** A row, which is also its own key in the maps. A lookup then follows few references, and a write changes no map. */
     private static final class Slot implements Comparable<Slot> {
+        private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
         private final Family family;
         private final byte[] key;
         private final int hash;
@@ -52,11 +54,14 @@ public final class RowCache {
             this.hash = hash(this.key);
         }
 
-        /** {@link Arrays#hashCode} has fewer than 10,000 values for the first 100,000 numbers in binary form. */
+        /**
+         * The first 100,000 numbers in binary form fall into fewer than 10,000 bins of a map, both with {@link Arrays#hashCode}
+         * and with a plain CRC. The multiplication spreads them.
+         */
         private static int hash(byte[] key) {
             CRC32C checksum = new CRC32C();
             checksum.update(key);
-            return (int) checksum.getValue();
+            return (int) (checksum.getValue() * GOLDEN_RATIO >>> Integer.SIZE);
         }
 
         long bytes() {
