@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * waits for one turn of each such connection, so the turns get shorter as more of them send. Thread-safe.
  */
 public final class SendTurns {
+    /** The bytes that the sending connections divide among their turns. */
     private static final int ROUND_BYTES = 256 << 10;
 
     /** Shorter turns would take too many system calls. */
